@@ -15,14 +15,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Iterates over a store's uncommitted changes merged with its committed entries, as of the iterator's creation.
  *
- * <p>The values of the changes are in their overlays until {@link #copyChanges}. Committed entries come from the backend, or from memory after {@link #detach}.
+ * <p>Unless a cursor has copied them, the values of the changes are in their overlays until {@link #copyChanges}. Committed entries come from the backend, or from memory after {@link #detach}.
  *
  * <p>A processor may pass it to one other thread. Calls of the backend hold the monitor, because reading a closed storage would crash the JVM.
  */
 final class MergedIterator implements StoreIterator {
-    private final List<Change> changes;
+    /** Null if {@code changes} has all of them. */
+    private final OverlayCursors.@Nullable Cursor cursor;
+
     private final Comparator<Bytes> order;
     private final Consumer<MergedIterator> onClose;
+    private List<Change> changes;
     private BytesIterator committed;
     private int nextChange;
     /** The current entry; null when exhausted. */
@@ -46,7 +49,23 @@ final class MergedIterator implements StoreIterator {
      * @param onClose called once, on the first close
      */
     MergedIterator(List<Change> changes, BytesIterator committed, boolean forward, Consumer<MergedIterator> onClose) {
+        this(changes, null, committed, forward, onClose);
+    }
+
+    /** Creates an iterator that reads the changes when it needs them, and closes their cursor. */
+    MergedIterator(
+            OverlayCursors.Cursor cursor, BytesIterator committed, boolean forward, Consumer<MergedIterator> onClose) {
+        this(cursor.next(), cursor, committed, forward, onClose);
+    }
+
+    private MergedIterator(
+            List<Change> changes,
+            OverlayCursors.@Nullable Cursor cursor,
+            BytesIterator committed,
+            boolean forward,
+            Consumer<MergedIterator> onClose) {
         this.changes = changes;
+        this.cursor = cursor;
         this.committed = committed;
         this.order = forward ? Comparator.naturalOrder() : Comparator.reverseOrder();
         this.onClose = onClose;
@@ -106,7 +125,7 @@ final class MergedIterator implements StoreIterator {
     }
 
     private @Nullable Entry findNext() {
-        while (nextChange < changes.size()) {
+        while (hasChange()) {
             Change change = changes.get(nextChange);
             int compared = committed.isValid() ? order.compare(committed.key(), change.key()) : 1;
             if (compared < 0) {
@@ -124,6 +143,14 @@ final class MergedIterator implements StoreIterator {
         return committed.isValid() ? takeCommitted() : null;
     }
 
+    private boolean hasChange() {
+        if (nextChange == changes.size() && cursor != null && !changes.isEmpty()) {
+            changes = cursor.next();
+            nextChange = 0;
+        }
+        return nextChange < changes.size();
+    }
+
     private Entry takeCommitted() {
         Entry taken = new Entry(committed.key(), committed.value());
         committed.advance();
@@ -133,7 +160,7 @@ final class MergedIterator implements StoreIterator {
     /** Copies the values of the remaining changes, so that the overlays may reuse their memory. */
     synchronized void copyChanges() {
         hasCopiedChanges = true;
-        for (int index = nextChange; index < changes.size(); index++) {
+        for (int index = nextChange; cursor == null && index < changes.size(); index++) {
             changes.set(index, changes.get(index).copy());
         }
     }
@@ -156,6 +183,9 @@ final class MergedIterator implements StoreIterator {
                 return;
             }
             closed = true;
+            if (cursor != null) {
+                cursor.close();
+            }
             committed.close();
         }
         onClose.accept(this);

@@ -19,7 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -43,7 +45,14 @@ public final class Overlay {
     /** The heap that a write takes beside its key and value: here, and as a table's cached update. */
     private static final int BYTES_PER_WRITE = 160;
 
+    /** The most writes that a slice has. A wider range is read by a cursor. */
+    private static final int MAX_SLICE = 16;
+
+    private static final long UNCOUNTED = Long.MIN_VALUE;
+
     private final Runnable copyOpenSlices;
+    private final OverlayCursors cursors =
+            new OverlayCursors((range, forward, maxChanges) -> first(range, null, forward, maxChanges));
     private final SpillArea spills;
     private final SpillArea.Account account;
     private final UndoLog undo;
@@ -64,6 +73,9 @@ public final class Overlay {
 
     private long spilledBytes;
     private byte @Nullable [] latestSpilledKey;
+
+    /** By how much the writes change the store's number of entries. It is kept from its first use on. */
+    private long addedEntries = UNCOUNTED;
 
     private int lastSerial;
     private int hidden;
@@ -168,6 +180,15 @@ public final class Overlay {
      * @param headersOfDeletion see {@link StoreWrite}
      */
     void put(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
+        if (cursors.hasUnfinished()) {
+            endSlices();
+            cursors.write(key, () -> buffer(key, value, timestamp, headersOfDeletion));
+        } else {
+            buffer(key, value, timestamp, headersOfDeletion);
+        }
+    }
+
+    private void buffer(Bytes key, byte @Nullable [] value, long timestamp, Header[] headersOfDeletion) {
         int hash = KeyBytes.hash(key.get());
         int slot = slots.slotOf(arena, key.get(), hash);
         int id = slots.get(slot);
@@ -223,7 +244,13 @@ public final class Overlay {
         }
     }
 
+    private void beforeUndo() {
+        cursors.finishAll();
+        addedEntries = UNCOUNTED;
+    }
+
     private void forget(byte[] key) {
+        beforeUndo();
         int slot = slots.slotOf(arena, key, KeyBytes.hash(key));
         int id = slots.get(slot);
         setHidden(id, true);
@@ -239,6 +266,7 @@ public final class Overlay {
         Header[] headers = headersOf(id);
         boolean wasHidden = writes.isHidden(id);
         return () -> {
+            beforeUndo();
             setValue(id, value);
             writes.setOrigin(id, timestamp, serial);
             setHeaders(id, headers);
@@ -270,7 +298,30 @@ public final class Overlay {
      * moves to a new key with each record, as a session does, would leave a trail that every search has to pass.
      */
     void hideDeletion(Bytes key) {
-        setHidden(idOf(key.get()), true);
+        if (cursors.hasUnfinished()) {
+            cursors.write(key, () -> setHidden(idOf(key.get()), true));
+        } else {
+            setHidden(idOf(key.get()), true);
+        }
+    }
+
+    /** Returns by how much the writes change the number of entries, given the values before them. Only the first call visits them. */
+    long addedEntries(Function<Bytes, byte @Nullable []> before) {
+        if (!isCounted()) {
+            var added = new AtomicLong();
+            forEachChange(write -> added.addAndGet(write.addedEntries(before.apply(write.key()))));
+            addedEntries = added.get();
+        }
+        return addedEntries;
+    }
+
+    /** Returns whether each write must be reported to {@link #count}. */
+    boolean isCounted() {
+        return addedEntries != UNCOUNTED;
+    }
+
+    void count(boolean existed, boolean exists) {
+        addedEntries += (exists ? 1 : 0) - (existed ? 1 : 0);
     }
 
     boolean hasHiddenDeletions() {
@@ -405,7 +456,7 @@ public final class Overlay {
     /** Returns the first write of a range in iteration order, or null. Does not scan the whole range. Read it before the next write. */
     @Nullable
     Change nearest(KeyRange range, boolean forward) {
-        List<Change> first = slice(range, null, forward, 1);
+        List<Change> first = first(range, null, forward, 1);
         Change older = spilled == null || range.isEmpty() ? null : spilled.nearest(range, forward);
         return Change.nearer(first.isEmpty() ? null : first.getFirst(), older, forward);
     }
@@ -420,21 +471,30 @@ public final class Overlay {
         return spilled == null || range.isEmpty() ? older : spilled.over(older, range, forward);
     }
 
-    /** Returns the writes on the heap in a range, in iteration order, for an iterator of the store. Linear in their number. */
-    List<Change> slice(KeyRange range, boolean forward) {
-        return slice(range, null, forward);
-    }
-
-    /** Like {@link #slice(KeyRange, boolean)}, but may leave out all but some windows. */
+    /**
+     * Returns the writes on the heap in a range, in iteration order, for an iterator of the store; null if they are so many that it
+     * should use a {@link #cursor}.
+     *
+     * @param windows the windows of one key, which are all that the iterator needs; null if it needs the whole range
+     */
+    @Nullable
     List<Change> slice(KeyRange range, @Nullable KeyWindows windows, boolean forward) {
-        List<Change> changes = slice(range, windows, forward, Integer.MAX_VALUE);
+        List<Change> changes = first(range, windows, forward, windows == null ? MAX_SLICE + 1 : Integer.MAX_VALUE);
+        if (windows == null && changes.size() > MAX_SLICE) {
+            return null;
+        }
         isSliced |= !changes.isEmpty();
         return changes;
     }
 
-    private List<Change> slice(KeyRange range, @Nullable KeyWindows windows, boolean forward, int maxChanges) {
+    /** Opens a cursor over the writes on the heap in a range. Its first portion must be read on the task's thread, since that may sort them. */
+    OverlayCursors.Cursor cursor(KeyRange range, boolean forward) {
+        return cursors.open(range, forward);
+    }
+
+    private List<Change> first(KeyRange range, @Nullable KeyWindows windows, boolean forward, int maxChanges) {
         List<Change> changes = new ArrayList<>();
-        if (slots.size() > 0) {
+        if (slots.size() > 0 && !range.isEmpty()) {
             scans.scan(range, windows, forward, id -> changes.add(change(id)) && changes.size() < maxChanges);
         }
         return changes;
@@ -470,6 +530,7 @@ public final class Overlay {
 
     private void freeHeap() {
         account.clear();
+        cursors.finishAll();
         scans.forget();
         if (keys.releaseArena() && !isQueried) {
             endSlices();

@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
@@ -115,6 +114,10 @@ public class TransactionalStore implements StoreBytes {
         if (prefetcher != null) {
             prefetcher.read(key);
         }
+        return valueOf(key);
+    }
+
+    private byte @Nullable [] valueOf(Bytes key) {
         Change write = open.find(key);
         return write != null ? write.value() : valueBeforeOpen(key);
     }
@@ -215,6 +218,9 @@ public class TransactionalStore implements StoreBytes {
         if (undo.isRecording()) {
             prepareUndo(key);
         }
+        if (open.isCounted()) {
+            open.count(valueOf(key) != null, value != null);
+        }
         open.put(key, value, current.timestamp(), headersOfDeletion);
         current.noteWrite(key.get().length + (value == null ? 0 : value.length));
         if (oftenKey != null && Arrays.equals(oftenKey.get(), key.get())) {
@@ -268,23 +274,22 @@ public class TransactionalStore implements StoreBytes {
     /** Like {@link #iterate}, but may leave out windows before a time, and all but the given ones of one key. */
     MergedIterator iterateSince(long fromMs, @Nullable KeyWindows windows, KeyRange range, boolean forward) {
         check();
-        List<Change> older =
-                committing == null || range.isEmpty() ? List.of() : committing.slice(range, windows, forward);
-        List<Change> newer = range.isEmpty() ? List.of() : open.slice(range, windows, forward);
+        List<Change> older = committing == null ? List.of() : committing.slice(range, windows, forward);
+        List<Change> newer = open.slice(range, windows, forward);
         BytesIterator base = windows == null
                 ? committed.iterateSince(fromMs, range, forward)
                 : committed.iterateWindows(windows, range, forward);
         if (committing != null) {
             base = committing.spilledOver(base, range, forward);
         }
-        if (!open.hasSpilled()) {
-            return track(MergedIterator.merge(older, newer, forward), base, forward);
+        if (older != null && newer != null && !open.hasSpilled()) {
+            return track(MergedIterator.merge(older, newer, forward), base, range, forward);
         }
-        if (!older.isEmpty()) {
-            // Nothing tells an inner iterator when the memory of its changes is reused.
-            base = new MergedIterator(older.stream().map(Change::copy).toList(), base, forward, _ -> {});
+        if (committing != null && (older == null || !older.isEmpty())) {
+            // A cursor copies its changes. Nothing tells an inner iterator when their memory is reused.
+            base = new MergedIterator(committing.cursor(range, forward), base, forward, _ -> {});
         }
-        return track(newer, open.spilledOver(base, range, forward), forward);
+        return track(newer, open.spilledOver(base, range, forward), range, forward);
     }
 
     /**
@@ -294,7 +299,10 @@ public class TransactionalStore implements StoreBytes {
     MergedIterator iterateOpen(@Nullable KeyWindows windows, KeyRange range, boolean forward) {
         check();
         return track(
-                open.slice(range, windows, forward), open.spilledOver(CopiedEntries.none(), range, forward), forward);
+                open.slice(range, windows, forward),
+                open.spilledOver(CopiedEntries.none(), range, forward),
+                range,
+                forward);
     }
 
     /**
@@ -305,8 +313,11 @@ public class TransactionalStore implements StoreBytes {
         return generation;
     }
 
-    private MergedIterator track(List<Change> changes, BytesIterator base, boolean forward) {
-        MergedIterator iterator = new MergedIterator(changes, base, forward, iterators::remove);
+    /** @param slice null to read the open transaction's writes with a cursor */
+    private MergedIterator track(@Nullable List<Change> slice, BytesIterator base, KeyRange range, boolean forward) {
+        MergedIterator iterator = slice == null
+                ? new MergedIterator(open.cursor(range, forward), base, forward, iterators::remove)
+                : new MergedIterator(slice, base, forward, iterators::remove);
         iterators.add(iterator);
         return iterator;
     }
@@ -347,9 +358,8 @@ public class TransactionalStore implements StoreBytes {
     public long approximateEntries() {
         check();
         lookups++;
-        var entries = new AtomicLong(committed.approximateEntries());
-        forEachUncommitted(write -> entries.addAndGet(write.addedEntries(committedValue(write.key()))));
-        return Math.max(0, entries.get());
+        long older = committing == null ? 0 : committing.addedEntries(this::committedValue);
+        return Math.max(0, committed.approximateEntries() + older + open.addedEntries(this::valueBeforeOpen));
     }
 
     /** Visits the last uncommitted write of each key. */

@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,6 +170,51 @@ final class OverlayModelTest {
     }
 
     @Test
+    void transactionsAreLarge_firstRowsAndCountsTakeLittleMemory() {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        int rows = 20_000;
+        int calls = 200;
+        IntStream.range(0, rows).forEach(number -> store.put(key(2 * number), new byte[10]));
+        store.freeze();
+        store.seal();
+        IntStream.range(0, rows).forEach(number -> store.put(key(2 * number + 1), new byte[10]));
+        store.iterate(KeyRange.ALL, true).close();
+        assertThat(store.approximateEntries()).isEqualTo(2L * rows);
+
+        long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
+        for (int call = 1; call <= calls; call++) {
+            try (MergedIterator first = store.iterate(KeyRange.ALL, false)) {
+                store.put(first.key(), null);
+            }
+            assertThat(store.approximateEntries()).isEqualTo(2L * rows - call);
+        }
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - allocatedBefore).isLessThan((long) calls * rows * 10);
+    }
+
+    @Test
+    void anotherThreadReadsAnIterator_whileRowsOutsideItsRangeChange_itGetsItsSnapshot() {
+        int rows = 20_000;
+        IntStream.range(0, rows).forEach(number -> store.put(key(rows + number), Ints.toByteArray(number)));
+        var random = new Random(1);
+
+        try (MergedIterator upper = store.iterate(KeyRange.ALL.from(key(rows)), true)) {
+            CompletableFuture<List<Integer>> read = CompletableFuture.supplyAsync(() -> {
+                List<Integer> values = new ArrayList<>();
+                for (; upper.isValid(); upper.advance()) {
+                    values.add(Ints.fromByteArray(upper.value()));
+                }
+                return values;
+            });
+            while (!read.isDone()) {
+                store.put(key(random.nextInt(rows)), random.nextBoolean() ? null : new byte[random.nextInt(50)]);
+            }
+
+            assertThat(read.join()).isEqualTo(IntStream.range(0, rows).boxed().toList());
+        }
+    }
+
+    @Test
     void unitOverwritesALargeRowOften_undoLogKeepsFewCopies() {
         undo.start();
         for (int write = 0; write < 100; write++) {
@@ -179,19 +226,22 @@ final class OverlayModelTest {
 
     private void write(Random random, int count) {
         for (int write = 0; write < count; write++) {
-            Bytes key = key(random.nextInt(KEYS));
-            byte[] value = new byte[random.nextInt(300) == 0 ? 70_000 : 300 * random.nextInt(8)];
-            Arrays.fill(value, (byte) ++timestamp);
-            if (random.nextInt(4) == 0) {
-                store.put(key, null);
-                current.remove(key);
-            } else {
-                store.put(key, value);
-                current.put(key, Bytes.wrap(value));
-            }
-            written.remove(key);
-            written.put(key, timestamp);
+            write(random, key(random.nextInt(KEYS)));
         }
+    }
+
+    private void write(Random random, Bytes key) {
+        byte[] value = new byte[random.nextInt(300) == 0 ? 70_000 : 300 * random.nextInt(8)];
+        Arrays.fill(value, (byte) ++timestamp);
+        if (random.nextInt(4) == 0) {
+            store.put(key, null);
+            current.remove(key);
+        } else {
+            store.put(key, value);
+            current.put(key, Bytes.wrap(value));
+        }
+        written.remove(key);
+        written.put(key, timestamp);
     }
 
     private void writeAndUndo(Random random) {
@@ -218,6 +268,13 @@ final class OverlayModelTest {
         boolean forward = random.nextBoolean();
         var expected = new TreeMap<>(forward ? current : current.descendingMap());
         MergedIterator rows = store.iterate(KeyRange.ALL, forward);
+        // As in a queue, the rows that were read change while the iterator is open.
+        for (int taken = random.nextInt(40); taken > 0 && !expected.isEmpty(); taken--) {
+            var first = expected.pollFirstEntry();
+            assertThat(Map.entry(rows.key(), Bytes.wrap(rows.value()))).isEqualTo(first);
+            rows.advance();
+            write(random, first.getKey());
+        }
         checksOfOpenIterators.add(() -> {
             try (rows) {
                 expected.forEach((key, value) -> {

@@ -71,7 +71,7 @@ final class OverlayScanTest {
     }
 
     private List<Bytes> visited() {
-        return store.open().slice(KeyRange.ALL, true).stream()
+        return store.open().slice(KeyRange.ALL, null, true).stream()
                 .map(PackedWrites.Change::key)
                 .toList();
     }
