@@ -44,12 +44,11 @@ public final class RememberedInputs {
     private final ListMultimap<Integer, Reader> readers = ArrayListMultimap.create();
 
     /**
-     * A processor that remembers the rows of a table.
+     * A processor that remembers the rows of a table. It gets the table's checks, even if they can reach no store.
      *
      * @param stores the first stores that its results reach
-     * @param needsChecks whether it must get the table's checks, even if they can reach no store
      */
-    public record Reader(String node, Role role, List<String> stores, boolean needsChecks) {}
+    public record Reader(String node, Role role, List<String> stores) {}
 
     RememberedInputs(Plan plan, TableRoles roles) {
         this.plan = plan;
@@ -160,11 +159,7 @@ public final class RememberedInputs {
         boolean isBeforeState = beforeState.contains(join.id());
         readers.put(
                 join.left(),
-                new Reader(
-                        join.names().registration().subscribe(),
-                        Role.SUBSCRIBER,
-                        List.of(responder.store()),
-                        isBeforeState));
+                new Reader(join.names().registration().subscribe(), Role.SUBSCRIBER, List.of(responder.store())));
         // The right side takes any tombstone without an old value for a check, so a mapping can hide a deletion too.
         if (storeOf(plan.node(join.right())).isEmpty()
                 && (isBeforeState || (join.relation().type().keepsLeft() && readWithState.contains(join.left())))) {
@@ -175,7 +170,7 @@ public final class RememberedInputs {
     private void add(TableNode operator, int input, String node, Role role) {
         List<String> stores = List.copyOf(firstStores.get(operator.id()));
         if (!stores.isEmpty()) {
-            readers.put(input, new Reader(node, role, stores, /* needsChecks= */ true));
+            readers.put(input, new Reader(node, role, stores));
         }
     }
 

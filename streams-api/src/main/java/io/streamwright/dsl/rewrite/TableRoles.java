@@ -144,9 +144,7 @@ public final class TableRoles {
                 default -> {}
             }
         }
-        inputs().readersOf(table).stream()
-                .filter(RememberedInputs.Reader::needsChecks)
-                .forEach(reader -> nodes.add(reader.node()));
+        inputs().readersOf(table).forEach(reader -> nodes.add(reader.node()));
         var branches = new CheckedBranches(nodes, stores);
         checked.put(table.id(), branches);
         return branches;

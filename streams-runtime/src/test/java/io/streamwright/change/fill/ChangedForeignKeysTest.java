@@ -88,6 +88,22 @@ final class ChangedForeignKeysTest extends OutputsFixture {
     }
 
     @Test
+    void filterIsTightened_formerResultsSubscriptionsAndNotesGo() {
+        Function<Long, View> above = minimum ->
+                (orders, products) -> to(join(orders.filter((_, order) -> order > minimum), products, this::lastDigit));
+        run(above.apply(0L), "a=11", "b=11", "c=201", "d=-1");
+        run(above.apply(0L), "d=-2");
+        assertThat(app.read("out")).hasSize(3);
+
+        run(above.apply(100L), "a=", "b=12", "d=");
+
+        assertExactly("{c=1201}");
+        assertThat(app.read("out")).noneMatch(result -> result.key().equals("d"));
+        assertThat(rowsIn(SUBSCRIPTIONS)).isOne();
+        assertThat(rowsIn(ADDED)).isOne();
+    }
+
+    @Test
     void rowIsWrittenAgain_followsOnlyItsNewRightRow() {
         run(by(this::lastDigit), "a=21");
         run(by(this::tens), "a=21");
