@@ -28,7 +28,8 @@ import java.util.Set;
  * <p>The left side of a foreign-key join always does, since a changed extractor cannot tell where a row has subscribed. Any other does only if
  * a deletion can reach it as a {@linkplain io.streamwright.dsl.operator.Change check}, and the stores behind it cannot settle that check. That
  * is so at a transformer, for which a tombstone is a call with effects of its own. It is also so where a join would make a value of the
- * check, and a transformer with state is needed to compute that value or to take it to a store.
+ * check, and a transformer with state is needed to compute that value or to take it to a store. And it is so on the right side of a foreign-key
+ * join whose results reach no store.
  *
  * <p>Used for one build, on one thread.
  */
@@ -156,13 +157,17 @@ public final class RememberedInputs {
 
     private void addReadersOf(ForeignKeyJoin join) {
         ForeignKeyJoin.Responder responder = join.names().responder();
-        boolean isBeforeState = beforeState.contains(join.id());
         readers.put(
                 join.left(),
                 new Reader(join.names().registration().subscribe(), Role.SUBSCRIBER, List.of(responder.store())));
         // The right side takes any tombstone without an old value for a check, so a mapping can hide a deletion too.
-        if (storeOf(plan.node(join.right())).isEmpty()
-                && (isBeforeState || (join.relation().type().keepsLeft() && readWithState.contains(join.left())))) {
+        if (storeOf(plan.node(join.right())).isPresent()) {
+            return;
+        }
+        if (!firstStores.containsKey(join.id())) {
+            readers.put(join.right(), new Reader(responder.all(), Role.RIGHT, List.of(responder.store())));
+        } else if (beforeState.contains(join.id())
+                || (join.relation().type().keepsLeft() && readWithState.contains(join.left()))) {
             add(join, join.right(), responder.all(), Role.RIGHT);
         }
     }

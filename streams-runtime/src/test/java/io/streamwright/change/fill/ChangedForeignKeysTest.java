@@ -104,6 +104,22 @@ final class ChangedForeignKeysTest extends OutputsFixture {
     }
 
     @Test
+    void rightFilterIsTightened_resultsOfUpdatedRowsGo() {
+        Function<Long, View> above = minimum ->
+                (orders, products) -> to(join(orders, products.filter((_, price) -> price > minimum), this::lastDigit));
+        write("others", "p3=5000", "p4=-1");
+        run(above.apply(0L), "a=11", "b=12", "c=13", "d=14");
+        write("others", "p4=-2");
+        run(above.apply(0L));
+        assertThat(app.read("out")).hasSize(isLeftJoin ? 4 : 3);
+
+        write("others", "p1=");
+        run(above.apply(3000L), "b=");
+
+        assertExactly(isLeftJoin ? "{a=11, c=5013, d=14}" : "{c=5013}");
+    }
+
+    @Test
     void rowIsWrittenAgain_followsOnlyItsNewRightRow() {
         run(by(this::lastDigit), "a=21");
         run(by(this::tens), "a=21");
