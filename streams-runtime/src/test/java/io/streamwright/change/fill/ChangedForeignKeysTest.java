@@ -1,9 +1,15 @@
 package io.streamwright.change.fill;
 
+import static com.google.common.base.Preconditions.checkState;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Longs;
 import io.streamwright.KeyValue;
+import io.streamwright.StreamsBuilder;
+import io.streamwright.Topology;
 import io.streamwright.change.correct.OutputsFixture;
+import io.streamwright.kstream.Consumed;
 import io.streamwright.kstream.Grouped;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
@@ -14,6 +20,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.Serializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -117,6 +128,75 @@ final class ChangedForeignKeysTest extends OutputsFixture {
         run(above.apply(3000L), "b=");
 
         assertExactly(isLeftJoin ? "{a=11, c=5013, d=14}" : "{c=5013}");
+    }
+
+    @Test
+    void foreignKeysNeedTheirHeaders_formerSubscriptionsGo() {
+        Function<Function<Long, String>, Topology> by = product -> {
+            var builder = new StreamsBuilder();
+            to(join(
+                    builder.table("orders", Materialized.as("orders")),
+                    builder.table(
+                            "others", Consumed.with(new KeysWithHeader(), Serdes.Long()), Materialized.as("others")),
+                    product));
+            return builder.build(settings);
+        };
+        write("orders", "a=51", "b=51", "c=51");
+        run(by.apply(this::lastDigit));
+        write("orders", "c=61");
+        run(by.apply(this::lastDigit));
+        assertThat(app.read("out")).hasSize(4);
+
+        write("orders", "a=", "b=51", "c=");
+        run(by.apply(_ -> null));
+        write("others", "p1=3000");
+        run(by.apply(_ -> null));
+
+        assertExactly(isLeftJoin ? "{b=51}" : "{}");
+        assertThat(rowsIn(SUBSCRIPTIONS)).isZero();
+    }
+
+    /** Like a serde with schema ids in headers, it cannot read a foreign key without its header. The header differs each time. */
+    private static final class KeysWithHeader implements Serde<String>, Serializer<String>, Deserializer<String> {
+        private final AtomicLong calls = new AtomicLong();
+
+        @Override
+        public byte[] serialize(String topic, String key) {
+            return key == null ? null : key.getBytes(UTF_8);
+        }
+
+        @Override
+        public byte[] serialize(String topic, Headers headers, String key) {
+            headers.add("schema", Longs.toByteArray(calls.incrementAndGet()));
+            return serialize(topic, key);
+        }
+
+        @Override
+        public String deserialize(String topic, byte[] key) {
+            return key == null ? null : new String(key, UTF_8);
+        }
+
+        @Override
+        public String deserialize(String topic, Headers headers, byte[] key) {
+            checkState(!topic.endsWith("-fk") || headers.lastHeader("schema") != null);
+            return deserialize(topic, key);
+        }
+
+        @Override
+        public Serializer<String> serializer() {
+            return this;
+        }
+
+        @Override
+        public Deserializer<String> deserializer() {
+            return this;
+        }
+
+        @Override
+        public void configure(Map<String, ?> settings, boolean isKey) {}
+
+        @Override
+        public void close() {}
     }
 
     @Test

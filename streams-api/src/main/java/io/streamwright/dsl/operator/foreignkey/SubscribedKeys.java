@@ -1,13 +1,20 @@
 package io.streamwright.dsl.operator.foreignkey;
 
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
+import com.google.common.primitives.Bytes;
+import io.streamwright.bytes.FieldBytes;
 import io.streamwright.dsl.operator.foreignkey.Subscription.Request;
 import io.streamwright.processor.api.ProcessingContext;
 import io.streamwright.processor.api.Record;
 import io.streamwright.topology.OperatorNotes;
 import io.streamwright.topology.RowMemory;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * hash {@link RowHash#RENEW}, which the right task sends back. The row then subscribes again or gets a tombstone. That result comes after the
  * last response from the former key, which passes for a current one if the row was written with the same value.
  *
- * <p>A note is the byte 1 and the serialized foreign key. It is empty for a row of a left join that has no foreign key.
+ * <p>A note is the byte 1 and the serialized foreign key. If the serializer has added headers, it is the byte 2, those headers as
+ * {@link FieldBytes} writes them, and the key. It is empty for a row of a left join that has no foreign key. Only keys are compared.
  *
  * <p>Confined to the task's thread.
  *
@@ -28,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscribedKeys<K, V, KO> {
     private static final byte[] NO_KEY = {};
     private static final byte HAS_KEY = 1;
+    private static final byte HAS_HEADERS = 2;
 
     private final RowMemory memory;
     private final SubscriptionFactory<K, V, KO> asking;
@@ -69,7 +78,7 @@ final class SubscribedKeys<K, V, KO> {
 
     @SuppressWarnings("unchecked") // the row is of the left table
     private byte @Nullable [] noteOfRow(Object key, Object value) {
-        return noteOf(new RecordHeaders(), asking.foreignKey((K) key, (V) value), true);
+        return noteOf(new Header[0], asking.foreignKey((K) key, (V) value), true);
     }
 
     /**
@@ -78,9 +87,9 @@ final class SubscribedKeys<K, V, KO> {
      * @param before the foreign key of the old value, which the caller leaves
      */
     void update(Record<K, ?> cause, @Nullable KO before, boolean hadRow, @Nullable KO now, boolean hasRow) {
-        Headers headers = new RecordHeaders(cause.headerArray()); // a serializer may add some
+        Header[] headers = cause.headerArray();
         byte[] former = replace(cause.key(), noteOf(headers, now, hasRow));
-        if (former != null && !Arrays.equals(former, noteOf(headers, before, hadRow))) {
+        if (former != null && !haveSameKey(former, noteOf(headers, before, hadRow))) {
             keyIn(headers, former)
                     .ifPresentOrElse(key -> leave(cause, key, RowHash.RENEW), () -> asking.renewAtCommit(cause));
         }
@@ -88,40 +97,76 @@ final class SubscribedKeys<K, V, KO> {
 
     /** Takes a renewal before it is sent. It causes no further one, which would never end if the extractor gave another key each time. */
     void renew(Record<K, ?> cause, @Nullable KO now) {
-        Headers headers = new RecordHeaders(cause.headerArray());
+        Header[] headers = cause.headerArray();
         byte[] former = replace(cause.key(), noteOf(headers, now, true));
         if (former != null) {
             keyIn(headers, former).ifPresent(key -> leave(cause, key, null));
         }
     }
 
-    /** Returns the former note if it was another. */
+    /** Returns the former note if it had another key. */
     private byte @Nullable [] replace(K key, byte @Nullable [] note) {
         byte[] former = memory.replace(key, note);
-        return Arrays.equals(former, note) ? null : former;
+        return former == null || haveSameKey(former, note) ? null : former;
     }
 
-    private byte @Nullable [] noteOf(Headers headers, @Nullable KO foreignKey, boolean hasRow) {
+    private static boolean haveSameKey(byte[] one, byte @Nullable [] other) {
+        if (other == null || one.length == 0 || other.length == 0) {
+            return Arrays.equals(one, other);
+        }
+        return Arrays.equals(one, keyOffsetIn(one), one.length, other, keyOffsetIn(other), other.length);
+    }
+
+    private byte @Nullable [] noteOf(Header[] given, @Nullable KO foreignKey, boolean hasRow) {
         if (foreignKey == null) {
             return hasRow && keepsUnmatched ? NO_KEY : null;
         }
+        Headers headers = new RecordHeaders(given);
         return memory.unlessFailing(() -> Optional.of(foreignKeys.bytes(headers, foreignKey)))
-                .map(SubscribedKeys::noteWith)
+                .map(key -> noteWith(key, addedTo(given, headers)))
                 .orElse(null);
     }
 
-    private static byte[] noteWith(byte[] foreignKey) {
-        byte[] note = new byte[1 + foreignKey.length];
-        note[0] = HAS_KEY;
-        System.arraycopy(foreignKey, 0, note, 1, foreignKey.length);
-        return note;
+    @SuppressWarnings("ReferenceEquality") // a header that replaces an equal one is added too
+    private static Header[] addedTo(Header[] given, Headers headers) {
+        Header[] all = headers.toArray();
+        int kept = 0;
+        for (Header header : given) {
+            kept += kept < all.length && all[kept] == header ? 1 : 0;
+        }
+        return kept == 0 ? all : Arrays.copyOfRange(all, kept, all.length);
     }
 
-    private Optional<KO> keyIn(Headers headers, byte[] note) {
-        return note.length == 0
-                ? Optional.empty()
-                : memory.unlessFailing(
-                        () -> Optional.of(foreignKeys.read(headers, Arrays.copyOfRange(note, 1, note.length))));
+    private static byte[] noteWith(byte[] foreignKey, Header[] added) {
+        if (added.length == 0) {
+            return Bytes.concat(new byte[] {HAS_KEY}, foreignKey);
+        }
+        ByteArrayDataOutput note = ByteStreams.newDataOutput();
+        note.write(HAS_HEADERS);
+        FieldBytes.write(note, added);
+        note.write(foreignKey);
+        return note.toByteArray();
+    }
+
+    private static int keyOffsetIn(byte[] note) {
+        ByteBuffer in = ByteBuffer.wrap(note);
+        var _ = readHeaders(in);
+        return in.position();
+    }
+
+    private static List<Header> readHeaders(ByteBuffer note) {
+        return note.get() == HAS_HEADERS ? List.of(FieldBytes.readHeaders(note)) : List.of();
+    }
+
+    private Optional<KO> keyIn(Header[] given, byte[] note) {
+        if (note.length == 0) {
+            return Optional.empty();
+        }
+        ByteBuffer in = ByteBuffer.wrap(note);
+        Headers headers = new RecordHeaders(given);
+        readHeaders(in).forEach(headers::add);
+        return memory.unlessFailing(
+                () -> Optional.of(foreignKeys.read(headers, FieldBytes.takeRequired(in, in.remaining()))));
     }
 
     private void leave(Record<K, ?> cause, KO foreignKey, @Nullable RowHash hash) {
