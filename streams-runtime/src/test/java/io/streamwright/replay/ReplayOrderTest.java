@@ -285,6 +285,32 @@ final class ReplayOrderTest {
         assertThat(statuses()).containsExactly(status);
     }
 
+    @ParameterizedTest
+    @CsvSource({"in, copy, true, UNORDERED", "rows, out, true, UNORDERED", "in, copy, false, REPLAYED"})
+    void inputHasGrownWithoutARescale_onlyANewerRecordOfTheMovedKeyStopsTheReplay(
+            String input, String to, boolean hasNewer, Status status) throws InterruptedException {
+        build(input, "fail", to);
+        write(input, 10, keyIn(1), "old");
+        run();
+        harness.log().topics().growTo(input, 2);
+        harness.write(input, List.of(new ProducerRecord<>(input, 1, 20L, hasNewer ? keyIn(1) : "other", "new")));
+        run();
+
+        assertThat(replay().contains(keyIn(1) + "=old")).isEqualTo(!hasNewer);
+        assertThat(statuses()).containsExactly(status);
+    }
+
+    @Test
+    void globalTableReadsAnOutput_keepsTheNewerRecord() throws InterruptedException {
+        builder.globalTable("out");
+        build("in", "fail", "out");
+        harness.write("in", "ann", "old", "bob", "old", "ann", "new");
+        run();
+
+        assertThat(replay()).containsExactly("ann=new", "bob=old");
+        assertThat(statuses()).containsExactly(Status.SUPERSEDED, Status.REPLAYED);
+    }
+
     private static String keyIn(int partition) {
         return IntStream.range(0, 100)
                 .mapToObj(number -> "key " + number)

@@ -8,6 +8,8 @@ import io.streamwright.change.replay.CopyPaths.Competitor;
 import io.streamwright.log.LogRecord;
 import io.streamwright.log.client.CommittedScan;
 import io.streamwright.log.client.EngineLog;
+import io.streamwright.log.client.KeyPartitioner;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +23,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a newer record may have a replayed record's key in a {@linkplain CopyPaths copy}, although it has another key or topic.
+ * Tells whether a newer record may have a replayed record's key in a {@linkplain CopyPaths copy}, although it has another key, topic or partition.
  * Within the replayed record's partition, offsets say which is newer. Elsewhere timestamps do, as for a task that reads several inputs, and
  * an equal one counts as newer.
  *
@@ -96,6 +98,10 @@ final class CompetingRecords {
         for (Competitor competitor : competitors) {
             int partitions =
                     log.topics().partitionCounts(Set.of(competitor.topic())).getOrDefault(competitor.topic(), 0);
+            if (competitor.equals(new Competitor(replays.getFirst().source().topic(), /* isOfAnyKey= */ false))) {
+                found.readMovedKeys(replays, partitions, log);
+                continue;
+            }
             for (int number = 0; number < partitions && outdated.size() < replays.size(); number++) {
                 found.read(new TopicPartition(competitor.topic(), number), competitor.isOfAnyKey(), replays, log)
                         .forEach(replay -> outdated.add(replay.id()));
@@ -108,6 +114,24 @@ final class CompetingRecords {
             found.add(replay.source(), replay.record());
         }
         return outdated;
+    }
+
+    /**
+     * Adds the records of the partitions to which the replays' keys hash now, since a topic may have grown without a rescale.
+     * {@link LaterRecords} searches their own partitions. Lost records raise no doubt here, as the producer may have another partitioner.
+     */
+    private void readMovedKeys(List<Replay> replays, int partitions, EngineLog log) {
+        Map<TopicPartition, List<Replay>> moved = new HashMap<>();
+        for (Replay replay : replays) {
+            byte[] key = replay.record().key();
+            if (key != null && partitions > 0) {
+                var present = new TopicPartition(replay.source().topic(), KeyPartitioner.partition(key, partitions));
+                if (!present.equals(replay.input())) {
+                    moved.computeIfAbsent(present, _ -> new ArrayList<>()).add(replay);
+                }
+            }
+        }
+        moved.forEach((partition, own) -> read(partition, /* isOfAnyKey= */ false, own, log));
     }
 
     /** Adds the records of a partition that may be newer than a replay, and returns the replays for which it may have lost some. */

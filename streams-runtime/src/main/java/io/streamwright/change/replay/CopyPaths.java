@@ -31,7 +31,7 @@ import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * Finds the copies of a replayed record. A copy is an output that the record reaches without passing a table, and in which only the last
- * record of a key counts, because an input of the record is compacted, or the output is compacted or a database's mirror.
+ * record of a key counts, because an input of the record is compacted, or the output is compacted, a database's mirror or the topic of a global store.
  *
  * <p><b>Rule: a replay writes to a copy unasked only if no newer record can have the same key there.</b> A newer record is a later one of its
  * key in its own topic, or one of the {@link CompetingRecords}. The first kind proves that the record is superseded in two cases: the topic
@@ -176,7 +176,10 @@ final class CopyPaths {
 
     private boolean keepsLastRecords(SinkNode sink, LogTopics topics) {
         return topology.outputsOf(Set.of(sink.name())).stream().anyMatch(topic -> isCompacted(topics, topic))
-                || topology.sources().stream().anyMatch(reader -> readsForMirror(reader, sink));
+                || topology.sources().stream().anyMatch(reader -> readsForMirror(reader, sink))
+                || topology.globals().stream()
+                        .flatMap(global -> global.sources().stream())
+                        .anyMatch(reader -> sink.topic().filter(reader::reads).isPresent());
     }
 
     private boolean readsForMirror(SourceNode reader, SinkNode writer) {
@@ -232,7 +235,7 @@ final class CopyPaths {
                         .allMatch(name -> isTable(name) || keepsNothing(name));
     }
 
-    /** Returns the records that may get a record's key in the topic of a sink, other than those of its key in its own topic. */
+    /** Returns the records that may get a record's key in the topic of a sink. */
     private Set<Competitor> competitorsIn(SinkNode copy, Start start, LogTopics topics) {
         Set<String> writers = topology.sinks().stream()
                 .filter(sink -> sink.equals(copy)
@@ -242,9 +245,7 @@ final class CopyPaths {
         var own = (SourceNode) node(start.source());
         boolean keepsKey = way(own.name(), writers).stream().allMatch(this::keepsKeys);
         Set<Competitor> competitors = new HashSet<>();
-        if (!keepsKey) {
-            competitors.add(new Competitor(start.topic(), /* isOfAnyKey= */ true));
-        }
+        competitors.add(new Competitor(start.topic(), /* isOfAnyKey= */ !keepsKey));
         // The records that pass its source are in the topics of that source.
         sourcesBefore(writers)
                 .filter(source -> source.equals(own)
