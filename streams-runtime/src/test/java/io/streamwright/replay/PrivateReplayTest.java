@@ -53,7 +53,6 @@ import io.streamwright.sink.SinkPosition;
 import io.streamwright.sink.SinkSystem;
 import io.streamwright.sink.SinkWriter;
 import io.streamwright.sink.TransactionalSink;
-import io.streamwright.state.KeyValueIterator;
 import io.streamwright.state.KeyValueStore;
 import io.streamwright.state.Stores;
 import io.streamwright.task.graph.SkipRecorder;
@@ -353,18 +352,16 @@ final class PrivateReplayTest {
         builder.addStateStore(
                 Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("held"), Serdes.String(), Serdes.String()));
         builder.stream("rows", Consumed.with(Serdes.String(), picky))
-                .process(UntilFlush::new, "held")
+                .processValues(UntilFlush::new, "held")
                 .toTable(Materialized.as("table"))
                 .toStream()
                 .to("out");
-        harness.write("rows", "ann", "bad", isSuperseded ? "ann" : "bob", "new", "flush", "");
+        harness.write("rows", "ann", "bad", isSuperseded ? "ann" : "bob", "new");
         run();
 
-        isFixed = true;
-        assertThat(DeadLetterQueue.of(settings).accepting("unordered-rows").replay(any -> true))
-                .isOne();
+        assertThat(fixAndReplay()).isOne();
         List<String> logged = warningsOfARun();
-        harness.write("rows", "flush", "");
+        harness.write("rows", "ann", "flush");
 
         assertThat(run()).containsEntry("ann", "bad");
         assertThat(logged)
@@ -372,17 +369,14 @@ final class PrivateReplayTest {
                 .allSatisfy(line -> assertThat(line).contains("[held]", "tables [table] and topics [out]"));
     }
 
-    private static final class UntilFlush extends ContextualProcessor<String, String, String, String> {
+    private static final class UntilFlush extends ContextualFixedKeyProcessor<String, String, String> {
         @Override
-        public void process(Record<String, String> record) {
+        public void process(FixedKeyRecord<String, String> record) {
             KeyValueStore<String, String> held = context().getStateStore("held");
-            if (!record.key().equals("flush")) {
+            if (record.value().equals("flush")) {
+                context().forward(record.withValue(held.get(record.key())));
+            } else {
                 held.put(record.key(), record.value());
-                return;
-            }
-            try (KeyValueIterator<String, String> rows = held.all()) {
-                rows.forEachRemaining(
-                        row -> context().forward(record.withKey(row.key).withValue(row.value)));
             }
         }
     }

@@ -311,6 +311,39 @@ final class ReplayOrderTest {
         assertThat(statuses()).containsExactly(Status.SUPERSEDED, Status.REPLAYED);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "fail byValue, new=new old=old, REPLAYED",
+        "fail topic byValue, new=new old=old, REPLAYED",
+        "fail process, all=new all=old, REPLAYED",
+        "fail repartition, ann=new, SUPERSEDED"
+    })
+    void tableFollowsARepartition_acceptedReplayIsSupersededOnlyIfItKeepsItsKey(
+            String steps, String results, Status status) throws InterruptedException {
+        after(steps, builder.stream("in")).toTable().toStream().to("out");
+        finish("out");
+        harness.write("in", "ann", "old", "ann", "new");
+        run();
+        replay();
+        assertThat(statuses()).containsExactly(Status.UNORDERED);
+
+        assertThat(replayUnordered()).containsExactly(results.split(" "));
+        assertThat(statuses()).containsExactly(status);
+    }
+
+    @Test
+    void onlyOneOfTwoTablesHasNewKeys_acceptedReplayReachesThatOne() throws InterruptedException {
+        KStream<String, String> events = after("fail", builder.stream("in"));
+        events.toTable().toStream().to("out");
+        after("byValue", events).toTable().toStream().to("out");
+        finish("out");
+        harness.write("in", "ann", "old", "ann", "new");
+        run();
+        replay();
+
+        assertThat(replayUnordered()).containsExactlyInAnyOrder("ann=new", "new=new", "old=old");
+    }
+
     private static String keyIn(int partition) {
         return IntStream.range(0, 100)
                 .mapToObj(number -> "key " + number)
@@ -342,6 +375,7 @@ final class ReplayOrderTest {
                 }
                 case "merge" -> stream.merge(builder.stream("other"));
                 case "selectKey" -> stream.selectKey((_, _) -> "all");
+                case "byValue" -> stream.selectKey((_, value) -> value);
                 case "flatMap" -> stream.flatMap((_, value) -> List.of(KeyValue.pair("all", value)));
                 case "flatMapValues" -> stream.flatMapValues(value -> List.of(value));
                 case "process" -> stream.process(ToOneKey::new);

@@ -310,7 +310,8 @@ final class CopyPaths {
                                                 topology.tables().ofStore(store).isPresent())));
     }
 
-    private boolean keepsKeys(String name) {
+    /** Returns whether a node forwards each record with the key that it had. */
+    boolean keepsKeys(String name) {
         return !(node(name) instanceof ProcessorNode processor)
                 || processor.work() instanceof ProcessorNode.FixedKey
                 || (!isTable(name)

@@ -151,6 +151,24 @@ final class RowPaths {
                 rowStoresBehind(start));
     }
 
+    /** Like {@link #from}, without the gates of tables in which a record may have another key than in its topic. */
+    Path withOwnKeys(String start, Predicate<String> keepsKeys) {
+        Path path = from(start);
+        Set<String> gates = new HashSet<>(path.gates);
+        for (String step : behind(start, this::isTable)) {
+            if (!keepsKeys.test(step) && !keepersBehind(step).isEmpty()) {
+                gates.removeIf(gate -> leadsTo(step, gate) || leadsTo(gate, step));
+            }
+        }
+        return new Path(
+                gates, path.userCode, path.isOrdered, path.hasOtherUses || !gates.equals(path.gates), path.stores);
+    }
+
+    private boolean leadsTo(String first, String last) {
+        return first.equals(last)
+                || (!isTable(first) && behind(first, this::isTable).contains(last));
+    }
+
     Optional<Bypass> bypassFrom(String start) {
         List<String> way = upToGates(start);
         Set<String> stores = new TreeSet<>();

@@ -88,6 +88,7 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     private final Set<String> lackedCalls = new HashSet<>();
     private final Output.Topic entries;
     private final Map<String, RowPaths.Path> paths = new HashMap<>();
+    private final Map<String, RowPaths.Path> acceptedPaths = new HashMap<>();
 
     /** For the key of each row in the batch, whether an input record has had it. */
     private final Map<RowKey, Boolean> isOvertaken = new HashMap<>();
@@ -267,8 +268,13 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         return !replay.isUpdate() && !pathOf(replay).gates().isEmpty();
     }
 
+    /** Only the user can tell whether a table behind a new key has a newer row, so an accepted replay gets there as an event. */
     private RowPaths.Path pathOf(Replay replay) {
-        return paths.computeIfAbsent(startOf(replay), feed.paths()::from);
+        RowPaths.Path path = paths.computeIfAbsent(startOf(replay), feed.paths()::from);
+        return replay.acceptsUnordered() && !isReplacedByEdit(replay, path)
+                ? acceptedPaths.computeIfAbsent(
+                        startOf(replay), start -> feed.paths().withOwnKeys(start, feed.copies()::keepsKeys))
+                : path;
     }
 
     private String startOf(Replay replay) {
@@ -450,19 +456,24 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     }
 
     private ReplayState outcomeOfRow(Replay replay, RowPaths.Path path) {
-        ReplayState outcome = outcomeAmongRecords(replay, path);
-        for (Map.Entry<String, Boolean> store : path.stores().entrySet()) {
-            EditMarks.Verdict edit =
-                    feed.edits().about(store.getKey(), replay.record().key(), replay.lastEdit());
-            boolean isDerived = store.getValue();
-            if (edit == EditMarks.Verdict.REPLACED && !isDerived) {
-                return ReplayState.SUPERSEDED;
-            }
-            if (edit != EditMarks.Verdict.UNTOUCHED && outcome == ReplayState.APPLIED && !replay.acceptsUnordered()) {
-                outcome = ReplayState.UNORDERED;
-            }
+        if (isReplacedByEdit(replay, path)) {
+            return ReplayState.SUPERSEDED;
         }
-        return outcome;
+        ReplayState outcome = outcomeAmongRecords(replay, path);
+        boolean isTouched =
+                path.stores().keySet().stream().anyMatch(store -> editOf(replay, store) != EditMarks.Verdict.UNTOUCHED);
+        return isTouched && outcome == ReplayState.APPLIED && !replay.acceptsUnordered()
+                ? ReplayState.UNORDERED
+                : outcome;
+    }
+
+    private boolean isReplacedByEdit(Replay replay, RowPaths.Path path) {
+        return Maps.filterValues(path.stores(), isDerived -> !isDerived).keySet().stream()
+                .anyMatch(store -> editOf(replay, store) == EditMarks.Verdict.REPLACED);
+    }
+
+    private EditMarks.Verdict editOf(Replay replay, String store) {
+        return feed.edits().about(store, replay.record().key(), replay.lastEdit());
     }
 
     private ReplayState outcomeAmongRecords(Replay replay, RowPaths.Path path) {
