@@ -21,7 +21,6 @@ import io.streamwright.kstream.KGroupedTable;
 import io.streamwright.kstream.KStream;
 import io.streamwright.kstream.KTable;
 import io.streamwright.kstream.Materialized;
-import io.streamwright.kstream.Produced;
 import io.streamwright.kstream.Repartitioned;
 import io.streamwright.log.client.EngineLog;
 import io.streamwright.log.client.KeyPartitioner;
@@ -286,12 +285,16 @@ final class PrivateReplayTest {
 
     @Test
     void processorHoldsRowsUntilTheCommit_onlyTheSupersededOneStaysOutOfItsTable() throws InterruptedException {
+        harness.log().topics().alterConfig("rows", Map.of("cleanup.policy", "compact"), Set.of());
         KStream<String, String> rows =
                 builder.stream("rows", Consumed.with(Serdes.String(), picky)).processValues(UntilCommit::new);
         rows.toTable(Materialized.with(Serdes.String(), Serdes.String()))
                 .toStream()
                 .to("out");
-        rows.selectKey((key, value) -> key + " was " + value).to("out", Produced.valueSerde(Serdes.String()));
+        rows.groupBy((key, value) -> key + " was " + value, Grouped.with(Serdes.String(), Serdes.String()))
+                .reduce((_, last) -> last)
+                .toStream()
+                .to("out");
         harness.write("rows", "bob", "bad", "ann", "bad", "cat", "bad", "ann", "new");
         run();
 
@@ -349,6 +352,7 @@ final class PrivateReplayTest {
     @ValueSource(booleans = {false, true})
     void processorStoresRowsForItsTable_warnsOfTheTableOnlyIfTheRowIsSuperseded(boolean isSuperseded)
             throws InterruptedException {
+        harness.log().topics().alterConfig("rows", Map.of("cleanup.policy", "compact"), Set.of());
         builder.addStateStore(
                 Stores.keyValueStoreBuilder(Stores.inMemoryKeyValueStore("held"), Serdes.String(), Serdes.String()));
         builder.stream("rows", Consumed.with(Serdes.String(), picky))

@@ -331,6 +331,20 @@ final class ReplayOrderTest {
         assertThat(statuses()).containsExactly(status);
     }
 
+    @ParameterizedTest
+    @CsvSource({"in, UNORDERED, ann=old", "rows, SUPERSEDED, ''"})
+    void filterBeforeATableHasDroppedTheLaterRecord_onlyARowIsSuperseded(String input, Status status, String results)
+            throws InterruptedException {
+        after("fail filter", builder.stream(input)).toTable().toStream().to("out");
+        finish("out");
+        harness.write(input, "ann", "old", "ann", "dropped");
+        run();
+
+        assertThat(replay()).isEmpty();
+        assertThat(statuses()).containsExactly(status);
+        assertThat(String.join(" ", replayUnordered())).isEqualTo(results);
+    }
+
     @Test
     void onlyOneOfTwoTablesHasNewKeys_acceptedReplayReachesThatOne() throws InterruptedException {
         KStream<String, String> events = after("fail", builder.stream("in"));

@@ -61,6 +61,10 @@ final class CopyPaths {
             "mapValuesBlocking",
             "mapValuesInBatches");
 
+    /** Those among them and among the lookups that drop no record. */
+    private static final Set<String> KEEPING =
+            Set.of("delay", "leftJoin", "mapValuesAsync", "mapValuesBlocking", "mapValuesInBatches");
+
     private static final Set<String> JOINS = Set.of("join", "leftJoin", "outerJoin");
 
     private final Blueprint topology;
@@ -125,7 +129,7 @@ final class CopyPaths {
     Copies copiesOf(Start start, LogTopics topics) {
         List<String> inputs = inputsOf(start, topics);
         boolean hasRows = inputs.stream().anyMatch(input -> isCompacted(topics, input));
-        boolean hasOnlyRows = hasRows && inputs.size() == 1 && copiesOneInput(start.source());
+        boolean hasOnlyRows = hasRows && hasOnlyRows(start, topics);
         Set<String> toStart = way(start.source(), Set.of(start.node()));
         boolean hasInputKey = !toStart.isEmpty() && toStart.stream().allMatch(this::keepsKeys);
 
@@ -152,6 +156,12 @@ final class CopyPaths {
             copies.forEach(sink -> competitors.addAll(competitorsIn(sink, start, topics)));
         }
         return new Copies(gates, doubtful, competitors);
+    }
+
+    /** Returns whether a record's topic has the rows of one compacted input, so that a later record replaces it even where that is dropped. Blocks. */
+    boolean hasOnlyRows(Start start, LogTopics topics) {
+        List<String> inputs = inputsOf(start, topics);
+        return inputs.size() == 1 && copiesOneInput(start.source()) && isCompacted(topics, inputs.getFirst());
     }
 
     private Set<String> exitsOf(Start start) {
@@ -318,6 +328,11 @@ final class CopyPaths {
                         && (COPYING.contains(methodOf(name))
                                 || JOINS.contains(methodOf(name))
                                 || methodOf(name).startsWith("flatMapValues")));
+    }
+
+    /** Returns whether a node forwards a record with the same key for each one that it gets. */
+    boolean passesEachKey(String name) {
+        return forwardsEachRecord(name) || (KEEPING.contains(methodOf(name)) && keepsKeys(name));
     }
 
     private boolean forwardsEachRecord(String name) {

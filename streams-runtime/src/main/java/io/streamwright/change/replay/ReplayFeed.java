@@ -97,7 +97,7 @@ public final class ReplayFeed {
         this.calls = Suppliers.memoize(() -> new CallPaths(topology));
         this.background = background;
         this.searches = MoreExecutors.newSequentialExecutor(background);
-        this.paths = Suppliers.memoize(() -> new RowPaths(topology));
+        this.paths = Suppliers.memoize(() -> new RowPaths(topology, copies()));
     }
 
     UpdatePaths updates() {

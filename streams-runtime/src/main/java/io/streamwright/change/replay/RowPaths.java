@@ -38,6 +38,7 @@ final class RowPaths {
     private static final Map<String, String> ORDERED = Map.of(DeadLetterHeaders.ROW, DeadLetterHeaders.ORDERED);
 
     private final Blueprint topology;
+    private final CopyPaths steps;
     private final Map<String, TopologyNode> nodes = new HashMap<>();
     private final ListMultimap<String, String> children = ArrayListMultimap.create();
     private final Map<String, Map<String, String>> descriptions = new ConcurrentHashMap<>();
@@ -70,8 +71,9 @@ final class RowPaths {
      */
     record Bypass(List<String> stores, List<String> tables, List<String> outputs) {}
 
-    RowPaths(Blueprint topology) {
+    RowPaths(Blueprint topology, CopyPaths steps) {
         this.topology = topology;
+        this.steps = steps;
         topology.subTopologies().forEach(part -> part.nodes().forEach(node -> nodes.put(node.name(), node)));
         for (TopologyNode node : nodes.values()) {
             node.parents().forEach(parent -> children.put(parent, node.name()));
@@ -112,7 +114,7 @@ final class RowPaths {
         if (!aggregationsOf(source).isEmpty()) {
             return Map.of();
         }
-        Path path = from(source);
+        Path path = replacedFrom(source, /* hasOnlyRows= */ false);
         if (!path.isOrdered) {
             return Map.of(DeadLetterHeaders.ROW, DeadLetterHeaders.UNORDERED);
         }
@@ -151,12 +153,18 @@ final class RowPaths {
                 rowStoresBehind(start));
     }
 
-    /** Like {@link #from}, without the gates of tables in which a record may have another key than in its topic. */
-    Path withOwnKeys(String start, Predicate<String> keepsKeys) {
+    /**
+     * Like {@link #from}, with only the gates of the tables in which a later record of its key has certainly replaced a record. Behind a new
+     * key it may have another row, and behind a filter of events none.
+     *
+     * @param hasOnlyRows see {@link CopyPaths#hasOnlyRows}
+     */
+    Path replacedFrom(String start, boolean hasOnlyRows) {
         Path path = from(start);
         Set<String> gates = new HashSet<>(path.gates);
         for (String step : behind(start, this::isTable)) {
-            if (!keepsKeys.test(step) && !keepersBehind(step).isEmpty()) {
+            boolean replaces = hasOnlyRows ? steps.keepsKeys(step) : steps.passesEachKey(step);
+            if (!replaces && !keepersBehind(step).isEmpty()) {
                 gates.removeIf(gate -> leadsTo(step, gate) || leadsTo(gate, step));
             }
         }

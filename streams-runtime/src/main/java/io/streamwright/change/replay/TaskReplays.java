@@ -88,7 +88,6 @@ public final class TaskReplays implements WorkSource, TransactionalState {
     private final Set<String> lackedCalls = new HashSet<>();
     private final Output.Topic entries;
     private final Map<String, RowPaths.Path> paths = new HashMap<>();
-    private final Map<String, RowPaths.Path> acceptedPaths = new HashMap<>();
 
     /** For the key of each row in the batch, whether an input record has had it. */
     private final Map<RowKey, Boolean> isOvertaken = new HashMap<>();
@@ -116,9 +115,14 @@ public final class TaskReplays implements WorkSource, TransactionalState {
      *
      * @param objections the records whose keys may have later ones in their own topics
      * @param contested those that have newer {@link CompetingRecords}
+     * @param replaced the ways to the tables in which a later record of its key replaces a row
      */
-    private record Findings(Map<HashCode, ReplayState> objections, Set<HashCode> contested, Map<Start, Copies> copies) {
-        static final Findings NONE = new Findings(Map.of(), Set.of(), Map.of());
+    private record Findings(
+            Map<HashCode, ReplayState> objections,
+            Set<HashCode> contested,
+            Map<Start, Copies> copies,
+            Map<Start, RowPaths.Path> replaced) {
+        static final Findings NONE = new Findings(Map.of(), Set.of(), Map.of(), Map.of());
     }
 
     private TaskReplays(ReplayFeed feed, TaskAccess task, TaskSkips skips, LackedUpdates lacked, LateReplays late) {
@@ -221,7 +225,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         awaitedOffset = loaded.awaitedOffset();
         batch = loaded.replays();
         List<Replay> rows = batch.stream()
-                .filter(replay -> replay.record().key() != null && isRow(replay))
+                .filter(replay -> replay.record().key() != null
+                        && !replay.isUpdate()
+                        && !wholePathOf(replay).gates().isEmpty())
                 .toList();
         Map<Start, List<Replay>> copied = batch.stream()
                 .filter(replay -> !replay.isUpdate())
@@ -233,13 +239,14 @@ public final class TaskReplays implements WorkSource, TransactionalState {
             }
         }
         recentInput = copied.isEmpty() ? null : new CompetingRecords(batch);
+        Set<Start> toTables = rows.stream().map(this::wayOf).collect(Collectors.toSet());
         findings = rows.isEmpty() && copied.isEmpty()
                 ? CompletableFuture.completedFuture(Findings.NONE)
-                : feed.lookUp(log -> search(rows, copied, log));
+                : feed.lookUp(log -> search(rows, toTables, copied, log));
     }
 
     /** Runs in the background. */
-    private Findings search(List<Replay> rows, Map<Start, List<Replay>> copied, EngineLog log) {
+    private Findings search(List<Replay> rows, Set<Start> toTables, Map<Start, List<Replay>> copied, EngineLog log) {
         Map<Start, Copies> copies = new HashMap<>();
         Set<Replay> searched = new LinkedHashSet<>(rows);
         Set<HashCode> contested = new HashSet<>();
@@ -253,7 +260,11 @@ public final class TaskReplays implements WorkSource, TransactionalState {
                 contested.addAll(CompetingRecords.search(replays, found.competitors(), log));
             }
         });
-        return new Findings(LaterRecords.objectionsTo(searched, log, feed.topic.applicationId()), contested, copies);
+        Map<Start, RowPaths.Path> replaced = Maps.toMap(
+                toTables,
+                start -> feed.paths().replacedFrom(start.node(), feed.copies().hasOnlyRows(start, log.topics())));
+        return new Findings(
+                LaterRecords.objectionsTo(searched, log, feed.topic.applicationId()), contested, copies, replaced);
     }
 
     private Start wayOf(Replay replay) {
@@ -268,13 +279,18 @@ public final class TaskReplays implements WorkSource, TransactionalState {
         return !replay.isUpdate() && !pathOf(replay).gates().isEmpty();
     }
 
-    /** Only the user can tell whether a table behind a new key has a newer row, so an accepted replay gets there as an event. */
+    /** Only the user can tell whether a table behind a new key or a filter has a newer row, so an accepted replay gets there as an event. */
     private RowPaths.Path pathOf(Replay replay) {
-        RowPaths.Path path = paths.computeIfAbsent(startOf(replay), feed.paths()::from);
-        return replay.acceptsUnordered() && !isReplacedByEdit(replay, path)
-                ? acceptedPaths.computeIfAbsent(
-                        startOf(replay), start -> feed.paths().withOwnKeys(start, feed.copies()::keepsKeys))
-                : path;
+        RowPaths.Path path = wholePathOf(replay);
+        return replay.acceptsUnordered() && !isReplacedByEdit(replay, path) ? replacedPathOf(replay) : path;
+    }
+
+    private RowPaths.Path wholePathOf(Replay replay) {
+        return paths.computeIfAbsent(startOf(replay), feed.paths()::from);
+    }
+
+    private RowPaths.Path replacedPathOf(Replay replay) {
+        return findings.join().replaced.getOrDefault(wayOf(replay), wholePathOf(replay));
     }
 
     private String startOf(Replay replay) {
@@ -460,6 +476,9 @@ public final class TaskReplays implements WorkSource, TransactionalState {
             return ReplayState.SUPERSEDED;
         }
         ReplayState outcome = outcomeAmongRecords(replay, path);
+        if (outcome == ReplayState.SUPERSEDED && !replacedPathOf(replay).gates().containsAll(path.gates())) {
+            return ReplayState.UNORDERED;
+        }
         boolean isTouched =
                 path.stores().keySet().stream().anyMatch(store -> editOf(replay, store) != EditMarks.Verdict.UNTOUCHED);
         return isTouched && outcome == ReplayState.APPLIED && !replay.acceptsUnordered()
